@@ -5,6 +5,8 @@
 #include "base/quick_hash.h"
 #include "base/xalloc.h"
 #include "model/attribute.h"
+#include "dns/name.h"
+#include "csv/cell.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -25,6 +27,7 @@ carrier_codes_make(void)
 	struct carrier_codes carriers = { .codes = json_object(),
 		.stems = json_object(),
 		.names = json_object(),
+		.names_by_code = json_object(),
 		.cache = xcalloc(CACHED_CODES, sizeof *carriers.cache) };
 
 	carrier_codes_add(&carriers, OCN_OTHER, blob_of_text(""));
@@ -37,6 +40,7 @@ carrier_codes_fini(struct carrier_codes *carriers)
 	json_decref(carriers->codes);
 	json_decref(carriers->stems);
 	json_decref(carriers->names);
+	json_decref(carriers->names_by_code);
 	free(carriers->cache);
 	*carriers = (struct carrier_codes){ .codes = NULL };
 }
@@ -54,12 +58,11 @@ cache_slot(const struct carrier_codes *carriers, struct blob text)
 	return &carriers->cache[mix_bytes(0, text) % CACHED_CODES];
 }
 
-void
-carrier_codes_add(struct carrier_codes *carriers, const char *ocn, struct blob name)
+static void
+add_code(struct carrier_codes *carriers, const char *ocn)
 {
-	char *folded = name.len > 0 ? text_fold(name) : NULL;
-
 	const struct blob code = blob_of_text(ocn);
+
 	if (code.len < OCN_TEXT) {
 		struct cached_code *slot = cache_slot(carriers, code);
 		slot->len = (uint8_t)code.len;
@@ -67,6 +70,16 @@ carrier_codes_add(struct carrier_codes *carriers, const char *ocn, struct blob n
 	}
 	json_object_set_new(carriers->codes, ocn, json_true());
 	json_object_set_new(carriers->stems, stem_of(ocn), json_string(ocn));
+}
+
+void
+carrier_codes_add(struct carrier_codes *carriers, const char *ocn, struct blob name)
+{
+	char *folded = name.len > 0 ? text_fold(name) : NULL;
+
+	add_code(carriers, ocn);
+	json_object_set_new(
+	    carriers->names_by_code, ocn, json_string(folded != NULL ? folded : ""));
 	if (folded != NULL) {
 		const bool is_shared = json_object_get(carriers->names, folded) != NULL;
 		json_object_set_new(
@@ -85,6 +98,55 @@ carrier_codes_has(const struct carrier_codes *carriers, struct blob text)
 	    blob_equal(text, (struct blob){ slot->text, slot->len }))
 		return true;
 	return json_object_getn(carriers->codes, (const char *)text.data, text.len) != NULL;
+}
+
+bool
+carrier_codes_knows(const struct carrier_codes *carriers, struct blob ocn)
+{
+	return json_object_getn(carriers->names_by_code, (const char *)ocn.data, ocn.len) != NULL;
+}
+
+void
+carrier_codes_name_new(struct carrier_codes *carriers, struct blob ocn, struct blob name)
+{
+	char *folded = carrier_codes_knows(carriers, ocn) ? NULL : text_fold(name);
+
+	if (folded != NULL)
+		json_object_setn_new(
+		    carriers->names_by_code, (const char *)ocn.data, ocn.len, json_string(folded));
+	free(folded);
+}
+
+static bool
+is_named(const struct carrier_codes *carriers, struct blob ocn, struct blob text)
+{
+	if (text.len == ocn.len && dns_equal(text.data, ocn.data, ocn.len))
+		return true;
+	const char *name = json_string_value(
+	    json_object_getn(carriers->names_by_code, (const char *)ocn.data, ocn.len));
+	char *folded = name != NULL && name[0] != '\0' ? text_fold(text) : NULL;
+	const bool is_same = folded != NULL && strcmp(folded, name) == 0;
+	free(folded);
+	return is_same;
+}
+
+bool
+carrier_codes_check_holder(const struct carrier_codes *carriers, struct blob text,
+    struct blob holder, struct reason *reason)
+{
+	struct reason fault = { "the row has no holder" };
+
+	if (holder.len > 0 && is_named(carriers, holder, text))
+		return true;
+	if (holder.len > 0)
+		reason_set(&fault, "this is not the name of the holder, %.*s", (int)holder.len,
+		    (const char *)holder.data);
+	reason_set(reason,
+	    "'%.*s': carrier: %.80s. To say who holds the numbers, use a column 'ocn'; for a "
+	    "supplier, "
+	    "use a label such as 'my-carrier'",
+	    cell_quoted_len(text), (const char *)text.data, fault.text);
+	return false;
 }
 
 /* Return the value in carriers->names for a text, or NULL if no carrier has that name. */
@@ -119,7 +181,8 @@ carrier_codes_read(
 		reason_set(reason, "several carriers have this name: write the carrier's code");
 	} else if (!ocn_is_valid(blob_of_text(out))) {
 		reason_set(reason,
-		    "expected an OCN: 1 to 16 characters of 0-9 and A-Z, or a carrier's name");
+		    "no carrier has this name: correct it, or write the carrier's code, which has "
+		    "1 to 16 characters of 0-9 and A-Z");
 	} else if (twin != NULL) {
 		reason_set(reason,
 		    "the code %s differs from %s only by leading zeros, which spreadsheets drop: "
@@ -127,7 +190,7 @@ carrier_codes_read(
 		    "add both",
 		    out, twin);
 	} else {
-		carrier_codes_add(carriers, out, blob_of_text(""));
+		add_code(carriers, out);
 		return true;
 	}
 	return false;

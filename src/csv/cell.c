@@ -5,10 +5,14 @@
 #include "csv/csv_write.h"
 #include "dns/rdata.h"
 #include "model/naptr.h"
+#include "csv/heading.h"
 
 #include <string.h>
 
-enum { QUOTED_MAX = 60 }; /* bytes */
+enum {
+	QUOTED_MAX = 60, /* bytes */
+	ANSWER_MAX = 16, /* bytes of a word such as "yes" */
+};
 
 int
 cell_quoted_len(struct blob text)
@@ -93,6 +97,99 @@ digits_are_valid(struct blob text)
 	return pool_digits_read(&digits, text);
 }
 
+struct value_check {
+	const struct csv_reader *reader;
+	struct subject subject;
+	struct reason error; /* "" while there is no error */
+};
+
+/* Whether the registry already has a cell's record at the row's name. For a block, the record
+ * may also be in the carrier's routing table entry for that prefix. */
+static bool
+is_stored(const struct value_check *check, bool is_private, const struct request_rr *rr)
+{
+	const struct csv_reader *reader = check->reader;
+	const struct csv_options *options = &reader->options;
+	struct blob ocn = cell_text(reader->columns[CSV_OCN]);
+
+	if (options->is_stored == NULL || tn_count(check->subject.tn) == 0)
+		return false;
+	struct owner owner = subject_owner(check->subject, "", "");
+	if (is_private)
+		owner = owner_join(whois_subtree, owner_blob(&owner));
+	if (options->is_stored(options->arg, owner_blob(&owner), rr->type, rr->rdata))
+		return true;
+	if (ocn.len == 0)
+		ocn = blob_of_text(reader->holder);
+	if (ocn.len == 0 && options->fallback != NULL)
+		ocn = blob_of_text(options->fallback);
+	if (!check->subject.is_block || !ocn_is_valid(ocn))
+		return false;
+	owner = entry_owner(check->subject.tn, ocn);
+	return options->is_stored(options->arg, owner_blob(&owner), rr->type, rr->rdata);
+}
+
+/* Return the first number or block of a line. If the line is a range, its cells are checked here
+ * only against this one. The registry's rules check them for the others later. */
+static struct subject
+first_subject(const struct csv_reader *reader)
+{
+	struct range range = reader->number.range;
+	struct subject first = { range.first, range.is_block };
+
+	if (reader->range_digits > 0) {
+		(void)range_next(&range, &first);
+		first.is_block = true;
+	}
+	return first;
+}
+
+/* Whether a text says why numbers are reserved, and not just whether. A tick, Y or N is one
+ * character, and a count or a date has no letter. */
+static bool
+is_reason(struct blob text)
+{
+	static const char *const answers[] = { "yes", "no", "true", "false", "on", "off", "none",
+		"null", "n/a", "not reserved", "unreserved", "free", "available", "ja", "nein",
+		"nee", "nej", "nei", "wahr", "falsch", "waar", "onwaar", "oui", "non", "vrai",
+		"faux", "si", "sim", "nao", "verdadero", "verdadeiro", "vero", "falso", "tak",
+		"nie", "ano", "ne", "da", "\u0434\u0430", "\u043d\u0435\u0442" };
+	size_t n_characters = 0;
+	bool has_letter = false;
+
+	/* Outside ASCII, each character counts as a letter. */
+	for (size_t i = 0; i < text.len; i++) {
+		const uint8_t c = dns_lower(text.data[i]);
+		has_letter |= (c >= 'a' && c <= 'z') || c >= 0x80;
+		n_characters += (c & 0xc0) != 0x80;
+	}
+	for (size_t i = 0; i < sizeof answers / sizeof answers[0] && text.len <= ANSWER_MAX; i++) {
+		if (heading_equals(text, blob_of_text(answers[i])))
+			return false;
+	}
+	return has_letter && n_characters > 1;
+}
+
+/* Check a cell of the column `reserved`. A stored reason passes, so that an export loads. */
+static enum status
+check_reserved(const struct csv_reader *reader, const struct field *field, struct row_error *error)
+{
+	const struct value_check check = { .reader = reader, .subject = first_subject(reader) };
+	const struct blob text = cell_text(field);
+	uint8_t rdata[ATTRIBUTE_RDATA_MAX];
+
+	if (blob_is(field->text, "-") || text.len > ROW_TEXT_MAX - strlen("reserved=") ||
+	    is_reason(text))
+		return OK;
+	const struct request_rr rr = { .type = TYPE_TXT,
+		.rdata = { rdata, attribute_write(rdata, ATTRIBUTE_RESERVED, text) } };
+	if (is_stored(&check, false, &rr))
+		return OK;
+	return cell_fail(error, reader, field,
+	    "expected the public reason why no carrier may have the number, such as 'emergency "
+	    "services', and not yes or no: for your own stock, use a label such as 'my-reserved'");
+}
+
 enum status
 cell_check_form(const struct csv_reader *reader, size_t i, struct row_error *error)
 {
@@ -127,6 +224,8 @@ cell_check_form(const struct csv_reader *reader, size_t i, struct row_error *err
 		error->advice = problem->advice;
 		return ERR_MALFORMED;
 	}
+	if (reader->kinds[i] == CSV_RESERVED)
+		return check_reserved(reader, field, error);
 	const struct form_check *check = &checks[reader->kinds[i]];
 	if (check->is_valid != NULL && !check->is_valid(cell_text(field)))
 		return cell_fail(error, reader, field, check->error);
@@ -142,38 +241,6 @@ cell_value(const struct csv_reader *reader, const struct field *field, enum valu
 	    memchr(text.data, '@', text.len) != NULL)
 		return value_from_text(form, text);
 	return json_sprintf("sip:{number}@%.*s", (int)text.len, (const char *)text.data);
-}
-
-struct value_check {
-	const struct csv_reader *reader;
-	struct subject subject;
-	struct reason error; /* "" while there is no error */
-};
-
-/* Whether the registry already has a cell's record at the row's name. For a block, the record
- * may also be in the carrier's routing table entry for that prefix. */
-static bool
-is_stored(const struct value_check *check, bool is_private, const struct request_rr *rr)
-{
-	const struct csv_reader *reader = check->reader;
-	const struct csv_options *options = &reader->options;
-	struct blob ocn = cell_text(reader->columns[CSV_OCN]);
-
-	if (options->is_stored == NULL || tn_count(check->subject.tn) == 0)
-		return false;
-	struct owner owner = subject_owner(check->subject, "", "");
-	if (is_private)
-		owner = owner_join(whois_subtree, owner_blob(&owner));
-	if (options->is_stored(options->arg, owner_blob(&owner), rr->type, rr->rdata))
-		return true;
-	if (ocn.len == 0)
-		ocn = blob_of_text(reader->holder);
-	if (ocn.len == 0 && options->fallback != NULL)
-		ocn = blob_of_text(options->fallback);
-	if (!check->subject.is_block || !ocn_is_valid(ocn))
-		return false;
-	owner = entry_owner(check->subject.tn, ocn);
-	return options->is_stored(options->arg, owner_blob(&owner), rr->type, rr->rdata);
 }
 
 enum status
@@ -204,21 +271,6 @@ check_change(struct value_sink *sink, struct request_rr rr)
 	if (cell_check_change(&rr, check->subject, is_private, &why) != OK &&
 	    !is_stored(check, is_private, &rr))
 		check->error = why;
-}
-
-/* Return the first number or block of a line. If the line is a range, its cells are checked here
- * only against this one. The registry's rules check them for the others later. */
-static struct subject
-first_subject(const struct csv_reader *reader)
-{
-	struct range range = reader->number.range;
-	struct subject first = { range.first, range.is_block };
-
-	if (reader->range_digits > 0) {
-		(void)range_next(&range, &first);
-		first.is_block = true;
-	}
-	return first;
 }
 
 enum status

@@ -348,6 +348,34 @@ is_first_line_a_row(const struct csv_reader *reader)
 	return 2 * n_digits > text.len && !is_e164;
 }
 
+/* Refuse a file that has no column for its numbers. The cause may be a rule of the column map. */
+static enum status
+fail_without_numbers(struct row_error *error, const struct csv_reader *reader)
+{
+	static const char *const needed[] = { "number", "block_first", "block_last",
+		"route_prefix" };
+
+	for (size_t i = 0; i < reader->n_fields; i++) {
+		const struct field *field = &reader->table.line.fields[i];
+		if (reader->column_names[i] != NULL || field->text.len == 0 ||
+		    field->text.data[0] == '#')
+			continue;
+		for (size_t k = 0; k < sizeof needed / sizeof needed[0]; k++) {
+			const int len = cell_quoted_len(field->text);
+			const char *heading = (const char *)field->text.data;
+			if (heading_equals(field->text, blob_of_text(needed[k])))
+				return csv_fail(error, reader, field,
+				    "a rule such as '*=" COLUMN_IGNORE
+				    "' also ignores the column '%.*s': add the rule '%.*s=%s', and "
+				    "one for each other column that you want",
+				    len, heading, len, heading, needed[k]);
+		}
+	}
+	return csv_fail(error, reader, NULL,
+	    "the file needs the column 'number', or both 'block_first' and 'block_last'; write a "
+	    "prefix in 'number', like +441134960*");
+}
+
 enum status
 csv_read_header(struct csv_reader *out, struct source *source, struct csv_options options,
     struct row_error *error)
@@ -377,8 +405,6 @@ csv_read_header(struct csv_reader *out, struct source *source, struct csv_option
 	if (status == OK && out->is_table)
 		return check_table(out, error);
 	if (status == OK && !has_numbers)
-		return csv_fail(error, out, NULL,
-		    "the file needs the column 'number', or both 'block_first' and "
-		    "'block_last'; write a prefix in 'number', like +441134960*");
+		return fail_without_numbers(error, out);
 	return status;
 }

@@ -584,6 +584,42 @@ copy_text(struct arena *arena, const struct field *field)
 						       arena_copy_blob(arena, cell_text(field));
 }
 
+/* Check the cells `carrier`, `from` and `origin`. Without a cell `ocn` beside them, they may well
+ * be an inventory's supplier, the beginning of a range, or a word such as "Native". If the row's
+ * holder is not known yet, leave `carrier` to the planner. */
+static enum status
+check_carriers(struct csv_reader *reader, struct row *row, struct row_error *error)
+{
+	static const enum csv_column coded[] = { CSV_FROM, CSV_ORIGIN };
+	struct carrier_codes *carriers = reader->options.carriers;
+	const bool has_own_ocn = cell_text(reader->columns[CSV_OCN]).len > 0;
+	struct reason why UNINITIALIZED;
+	struct blob ocn;
+
+	/* A list of ports may delete a port that never arrived here, nor did its carrier. */
+	const bool needs_known = !has_own_ocn && !row->is_delete;
+	for (size_t i = 0; i < sizeof coded / sizeof coded[0] && needs_known; i++) {
+		const struct field *field = reader->columns[coded[i]];
+		if (ocn_is_valid(cell_text(field)) &&
+		    !carrier_codes_knows(carriers, cell_text(field)))
+			return cell_fail(error, reader, field,
+			    "no carrier has this code: correct it, or put # before the column's "
+			    "name "
+			    "if it means something else");
+	}
+	if (row->carrier.len == 0)
+		return OK;
+	if (row_ocn(row, &ocn) != NULL) {
+		carrier_codes_name_new(carriers, ocn, row->carrier);
+	} else if (!is_reserved(reader)) {
+		row->holder_name = row->carrier;
+		return OK;
+	}
+	if (has_own_ocn || carrier_codes_check_holder(carriers, row->carrier, ocn, &why))
+		return OK;
+	return csv_fail(error, reader, reader->columns[CSV_CARRIER], "%s", why.text);
+}
+
 enum status
 csv_read_subject(struct csv_reader *reader, struct subject *out, struct row_error *error)
 {
@@ -667,6 +703,8 @@ csv_make_row(struct csv_reader *reader, struct row *out, struct subject subject,
 	if (reader->is_unchecked && (status != OK || builder.has_bad_value) &&
 	    check_cells(reader, true, error) != OK)
 		status = ERR_MALFORMED;
+	if (status == OK)
+		status = check_carriers(reader, out, error);
 	const struct blob since = cell_text(columns[CSV_SINCE]);
 	if (status == OK && since.len > 0) {
 		row_add_attribute(out, arena, out->name, ROW_TTL, ATTRIBUTE_SINCE, since);

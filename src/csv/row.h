@@ -49,8 +49,10 @@ struct row {
 	/* How many digits `block_first` and `block_last` have, or 0 if the row is not from such a
 	 * range. */
 	unsigned range_digits;
-	struct blob from;     /* the OCN that the file expects as the present holder, or empty */
-	struct blob carrier;  /* the name of the row's carrier, or empty */
+	struct blob from;    /* the OCN that the file expects as the present holder, or empty */
+	struct blob carrier; /* the name of the row's carrier, or empty */
+	/* The same name, if the row has no ocn= and so must name the present holder; or empty. */
+	struct blob holder_name;
 	struct blob spelling; /* the number as the file spells it, for errors; may be empty */
 	struct row_record *records;
 	size_t n;

@@ -523,7 +523,7 @@ rows_equal(const struct row *a, const struct row *b)
 	const struct digits_range lengths[] = { row_lengths(a), row_lengths(b) };
 	bool is_equal = a->n == b->n && lengths[0].min == lengths[1].min &&
 	    lengths[0].max == lengths[1].max && a->is_delete == b->is_delete &&
-	    blob_equal(a->from, b->from);
+	    blob_equal(a->from, b->from) && blob_equal(a->holder_name, b->holder_name);
 
 	for (size_t i = 0; i < a->n && is_equal; i++) {
 		const struct request_rr *x = &a->records[i].rr;

@@ -21,6 +21,8 @@ enum { HEAD_MAX = 80 }; /* the most bytes that the varints of a row or a record 
 
 enum { BUFFER_LEN = 128 * 1024 }; /* bytes of one write to the file */
 
+enum { IS_DELETE = 1, HAS_HOLDER_NAME = 2 }; /* the flags of a row */
+
 /* What a record's owner begins with. The encoding has only the rest of it. */
 enum owner_start { START_NOTHING, START_NAME, START_WHOIS };
 
@@ -140,7 +142,8 @@ append(struct spool *spool, const struct writer *w)
 void
 spool_add(struct spool *spool, struct arena *arena, const struct row *row, unsigned tag)
 {
-	size_t cap = HEAD_MAX + row->name.len + row->from.len + row->spelling.len;
+	size_t cap =
+	    HEAD_MAX + row->name.len + row->from.len + row->holder_name.len + row->spelling.len;
 	struct blob rest = row->name;
 	struct tn tn = { 0 };
 
@@ -153,13 +156,16 @@ spool_add(struct spool *spool, struct arena *arena, const struct row *row, unsig
 	struct writer w = writer_make(arena_alloc(arena, cap), cap);
 	write_head(&w, (struct row_head){ tn, row->at.line, 0 });
 	write_u8(&w, (uint8_t)tag);
-	write_u8(&w, row->is_delete);
+	write_u8(&w,
+	    (row->is_delete ? IS_DELETE : 0) | (row->holder_name.len > 0 ? HAS_HOLDER_NAME : 0));
 	write_u8(&w, (uint8_t)row->digits.min);
 	write_u8(&w, (uint8_t)row->digits.max);
 	write_u8(&w, (uint8_t)row->range_digits);
 	write_varint(&w, row->at.column);
 	write_blob(&w, rest);
 	write_blob(&w, row->from);
+	if (row->holder_name.len > 0)
+		write_blob(&w, row->holder_name);
 	write_blob(&w, row->spelling);
 	write_varint(&w, row->n);
 	for (size_t i = 0; i < row->n; i++) {
@@ -229,7 +235,8 @@ spool_get(const struct spool *spool, struct arena *arena, struct row *out, uint6
 		(void)read_head(&r);
 	}
 	const unsigned tag = read_u8(&r);
-	*out = (struct row){ .is_delete = read_u8(&r) != 0 };
+	const unsigned flags = read_u8(&r);
+	*out = (struct row){ .is_delete = (flags & IS_DELETE) != 0 };
 	out->digits.min = read_u8(&r);
 	out->digits.max = read_u8(&r);
 	out->range_digits = read_u8(&r);
@@ -239,6 +246,8 @@ spool_get(const struct spool *spool, struct arena *arena, struct row *out, uint6
 	out->name =
 	    concatenate(arena, (struct blob){ digits, len }, read_blob(&r, read_varint(&r)));
 	out->from = read_blob(&r, read_varint(&r));
+	if ((flags & HAS_HOLDER_NAME) != 0)
+		out->holder_name = read_blob(&r, read_varint(&r));
 	out->spelling = read_blob(&r, read_varint(&r));
 	out->n = out->cap = read_varint(&r);
 	out->records = arena_alloc(arena, out->n * sizeof *out->records);

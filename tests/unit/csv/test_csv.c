@@ -102,7 +102,9 @@ TEST(csv_read__quoted__quotes_removed)
 #define AFTER_QUOTE                                                                                \
 	"expected a separator or the end of the line after the closing quote: if the cell "        \
 	"begins with a quote, enclose it in quotes and write its own quotes twice"
-#define NO_OCN "ocn: expected an OCN: 1 to 16 characters of 0-9 and A-Z, or a carrier's name"
+#define NO_OCN                                                                                     \
+	"ocn: no carrier has this name: correct it, or write the carrier's code, which has 1 to "  \
+	"16 characters of 0-9 and A-Z"
 
 /* RFC 4180 2.6. No line of a quoted field passes for a row, even after an error. */
 TEST(csv_read__line_break_in_quotes__one_row)

@@ -50,6 +50,7 @@ varied_row(struct arena *arena, unsigned i)
 	row.is_delete = i % 2 == 0;
 	row.digits = (struct digits_range){ i % 5, i % 16 };
 	row.range_digits = i % 13;
+	row.holder_name = blob_of_text(i % 4 < 2 ? "Beta" : "");
 	row.from = blob_of_text(i % 3 == 0 ? "B" : "");
 	row_add(&row, arena,
 	    (struct request_rr){ owner_blob(&whois), TYPE_LOC, CLASS_ANY, 0, { zeros, 0 } },
@@ -67,6 +68,7 @@ assert_rows_equal(const struct row *a, const struct row *b)
 	assert_true(blob_equal(a->name, b->name) && blob_equal(a->from, b->from));
 	assert_true(a->at.line == b->at.line && a->at.column == b->at.column);
 	assert_true(a->digits.min == b->digits.min && a->digits.max == b->digits.max);
+	assert_true(blob_equal(a->holder_name, b->holder_name));
 	assert_int_equal(a->range_digits, b->range_digits);
 	assert_int_equal(a->is_delete, b->is_delete);
 	assert_int_equal(a->n, b->n);
