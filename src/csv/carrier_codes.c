@@ -4,9 +4,9 @@
 #include "base/fold.h"
 #include "base/quick_hash.h"
 #include "base/xalloc.h"
-#include "model/attribute.h"
-#include "dns/name.h"
 #include "csv/cell.h"
+#include "dns/name.h"
+#include "model/attribute.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -143,8 +143,7 @@ carrier_codes_check_holder(const struct carrier_codes *carriers, struct blob tex
 		    (const char *)holder.data);
 	reason_set(reason,
 	    "'%.*s': carrier: %.80s. To say who holds the numbers, use a column 'ocn'; for a "
-	    "supplier, "
-	    "use a label such as 'my-carrier'",
+	    "supplier, use a label such as 'my-carrier'",
 	    cell_quoted_len(text), (const char *)text.data, fault.text);
 	return false;
 }

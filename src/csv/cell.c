@@ -3,9 +3,9 @@
 
 #include "base/text.h"
 #include "csv/csv_write.h"
+#include "csv/heading.h"
 #include "dns/rdata.h"
 #include "model/naptr.h"
-#include "csv/heading.h"
 
 #include <string.h>
 

@@ -604,8 +604,7 @@ check_carriers(struct csv_reader *reader, struct row *row, struct row_error *err
 		    !carrier_codes_knows(carriers, cell_text(field)))
 			return cell_fail(error, reader, field,
 			    "no carrier has this code: correct it, or put # before the column's "
-			    "name "
-			    "if it means something else");
+			    "name if it means something else");
 	}
 	if (row->carrier.len == 0)
 		return OK;

@@ -10,8 +10,8 @@
 #include "base/sys/file.h"
 #include "base/text.h"
 #include "base/xalloc.h"
-#include "csv/values.h"
 #include "csv/date_spelling.h"
+#include "csv/values.h"
 
 #include <inttypes.h>
 #include <stdlib.h>

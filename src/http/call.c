@@ -11,11 +11,11 @@
 #include "base/text.h"
 #include "base/xalloc.h"
 #include "crypto/crypto.h"
+#include "csv/date_spelling.h"
 #include "csv/values.h"
 #include "replica/intake/account_quota.h"
 #include "replica/intake/update_report.h"
 #include "serving/no_engine.h"
-#include "csv/date_spelling.h"
 
 #include <inttypes.h>
 #include <poll.h>

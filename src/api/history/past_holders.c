@@ -8,9 +8,9 @@
 #include "base/rfc3339.h"
 #include "api/numbers/number_lookup.h"
 #include "base/text.h"
+#include "csv/date_spelling.h"
 #include "replica/engine.h"
 #include "storage/code_reuse.h"
-#include "csv/date_spelling.h"
 
 #include <string.h>
 

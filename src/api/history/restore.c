@@ -5,12 +5,12 @@
 #include "api/history/restore.h"
 
 #include "base/rfc3339.h"
+#include "csv/date_spelling.h"
 #include "model/account.h"
 #include "model/key.h"
 #include "replica/engine.h"
 #include "replica/service/service.h"
 #include "storage/code_reuse.h"
-#include "csv/date_spelling.h"
 
 #include <string.h>
 

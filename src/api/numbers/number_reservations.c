@@ -7,9 +7,9 @@
 
 #include "base/rfc3339.h"
 #include "base/text.h"
+#include "csv/date_spelling.h"
 #include "dns/rdata.h"
 #include "model/attribute.h"
-#include "csv/date_spelling.h"
 
 #include <string.h>
 

@@ -14,11 +14,11 @@
 #include "base/text.h"
 #include "crypto/crypto.h"
 #include "crypto/key_file.h"
+#include "csv/date_spelling.h"
 #include "dns/rdata.h"
 #include "model/event.h"
 #include "model/attribute.h"
 #include "replica/service/service.h"
-#include "csv/date_spelling.h"
 
 #include <string.h>
 

@@ -2,9 +2,9 @@
  * into one API call. */
 #include "e164ctl/input/number_list.h"
 
+#include "base/text.h"
 #include "e164ctl/input/list_file.h"
 #include "e164ctl/output/answer.h"
-#include "base/text.h"
 
 #include <ctype.h>
 #include <inttypes.h>
