@@ -12,7 +12,7 @@
 
 /* A worksheet's CSV has these letters (src/workbook/README.md). */
 enum note_kind {
-	NOTE_NONE,
+	NOTE_NONE = 0,
 	NOTE_ERROR = 'e',    /* the cell of a text file is an error value, which the text repeats */
 	NOTE_REFUSED = 'r',  /* the text says why the workbook's cell cannot be read */
 	NOTE_REPEATED = 'm', /* it has the value of a merged cell above, whose range the text is */

@@ -32,7 +32,8 @@ enum {
 };
 
 /* The descriptors of the child. */
-enum { FD_WORKBOOK, FD_CSV, FD_REPORT, FD_PROGRAM, N_FDS, FD_LIFELINE = N_FDS };
+enum { FD_WORKBOOK, FD_CSV, FD_REPORT, FD_PROGRAM, N_FDS };
+enum { FD_LIFELINE = N_FDS };
 
 /* The Python program that converts a workbook to CSV: two modules, with a NUL between them. */
 static const uint8_t program[] = {
