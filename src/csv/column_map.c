@@ -41,6 +41,13 @@ column_map_find(const char *map, struct blob heading)
 	return blob_of_text("");
 }
 
+bool
+column_map_ignores_others(const char *map)
+{
+	return map != nullptr &&
+	    is_same(column_map_find(map, blob_of_text("*")), blob_of_text(COLUMN_IGNORE));
+}
+
 /* Find the column that a rule names. @param key a heading or a position. */
 static bool
 find_column(size_t *out, const char *key, const struct fields_record *header, struct reason *reason)

@@ -36,4 +36,7 @@ MUST_CHECK bool column_map_apply(
  * that heading. The result points into `map`. */
 struct blob column_map_find(const char *map, struct blob heading);
 
+/* Whether a map has the rule "*=ignore". @param map may be NULL. */
+bool column_map_ignores_others(const char *map);
+
 #endif

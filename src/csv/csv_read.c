@@ -10,6 +10,7 @@
 #include "base/compiler.h"
 #include "base/text.h"
 #include "csv/cell.h"
+#include "csv/column_map.h"
 #include "csv/typed.h"
 #include "dns/rdata.h"
 #include "model/attribute.h"
@@ -311,7 +312,7 @@ next_subject(struct csv_reader *reader, struct subject *out)
 	return true;
 }
 
-/* Whether a line has text only in ignored columns, such as a remark between a sheet's rows. */
+/* Whether a line has text only in ignored columns, such as a remark or a line counter. */
 static bool
 is_remark(const struct csv_reader *reader)
 {
@@ -323,19 +324,25 @@ is_remark(const struct csv_reader *reader)
 }
 
 /* Give a line as many cells as the headings have. Missing cells are empty, and extra ones must
- * be. */
+ * be, unless they are in a worksheet's ignored columns. In a text file, they may show that a stray
+ * separator has moved the other cells. */
 static enum status
 fit_to_headings(struct csv_reader *reader, struct row_error *error)
 {
 	struct fields_record *line = &reader->table.line;
+	const bool is_worksheet = reader->table.source->is_worksheet;
 
 	for (size_t i = reader->n_fields; i < line->n; i++) {
-		if (line->fields[i].text.len > 0)
-			return csv_fail(error, reader, &line->fields[i],
-			    "the line has text in column %zu, but the headings end with column "
-			    "%zu: "
-			    "quote a cell that contains the separator",
-			    i + 1, reader->n_fields);
+		if (line->fields[i].text.len == 0)
+			continue;
+		if (is_worksheet && column_map_ignores_others(reader->options.column_map))
+			break;
+		return csv_fail(error, reader, &line->fields[i],
+		    "the line has text in column %zu, but the headings end with column %zu: %s",
+		    i + 1, reader->n_fields,
+		    is_worksheet ?
+			"clear the cell, or give its column a heading that begins with #" :
+			"quote a cell that contains the separator");
 	}
 	for (size_t i = line->n; i < reader->n_fields; i++)
 		line->fields[i] = (struct field){ blob_of_text(""), line->fields[i - 1].at };
@@ -419,7 +426,7 @@ read_line(struct csv_reader *reader, struct row_error *error)
 	reader->is_line_unused = false;
 	if (status == OK)
 		status = fit_to_headings(reader, error);
-	if (status != OK || (is_sheet && is_remark(reader)))
+	if (status != OK || is_remark(reader))
 		return status;
 	remove_separators(reader);
 	typed_read(reader);

@@ -23,8 +23,21 @@ names_numbers(const void *arg, struct blob heading)
 	return heading.data[0] != '#' && heading_equals(heading, blob_of_text("number"));
 }
 
+/* Note which headings of the current line begin with #. An error such as #REF! does not count. */
 static void
-note_columns(struct list_reader *reader, const char *rule)
+note_ignored(struct list_reader *reader)
+{
+	const struct fields_record *line = &reader->table.line;
+
+	for (size_t i = 0; i < line->n; i++) {
+		const struct blob heading = line->fields[i].text;
+		reader->is_ignored[i] = i != reader->number && heading.len > 0 &&
+		    heading.data[0] == '#' && !note_is_fault(fields_note(line, i));
+	}
+}
+
+static enum status
+note_columns(struct list_reader *reader, const char *rule, struct row_error *error)
 {
 	const struct fields_record *line = &reader->table.line;
 	char lowered[FIELDS_BYTES_MAX + 1];
@@ -34,16 +47,31 @@ note_columns(struct list_reader *reader, const char *rule)
 		const char *name = csv_name_of(lowered, line->fields[i].text);
 		const bool has_numbers = rule != NULL ? names_numbers(rule, line->fields[i].text) :
 							strcmp(name, "number") == 0;
-		if (has_numbers && reader->number == FIELDS_MAX)
-			reader->number = i;
+		size_t *column;
+		reader->is_understood[i] = csv_is_column(name);
+		if (has_numbers)
+			column = &reader->number;
 		else if (strcmp(name, "number_last") == 0)
-			reader->last = i;
+			column = &reader->last;
 		else if (strcmp(name, "code") == 0)
-			reader->code = i;
-		reader->is_understood[i] = name[0] == '#' || csv_is_column(name);
+			column = &reader->code;
+		else
+			continue;
+		if (*column != FIELDS_MAX) {
+			*error = (struct row_error){ .path = reader->source.path,
+				.at = line->fields[i].at };
+			reason_set(&error->reason,
+			    "the file has two columns '%s': make them one, or put # before the "
+			    "heading of one to ignore it",
+			    has_numbers ? "number" : name);
+			return ERR_IO;
+		}
+		*column = i;
 	}
 	if (reader->number == FIELDS_MAX)
 		reader->number = 0;
+	note_ignored(reader);
+	return OK;
 }
 
 static size_t
@@ -146,8 +174,7 @@ list_open(struct list_reader *out, const char *path, const char *rule, struct ta
 	}
 	if (heading_use(&out->table, &heading, error) != OK || table_read(&out->table, error) != OK)
 		return ERR_IO;
-	note_columns(out, rule);
-	return OK;
+	return note_columns(out, rule, error);
 }
 
 /* Copy the last digits of a text, at most `n` of them. @return how many digits the text has. */
@@ -226,7 +253,8 @@ read_cells(struct list_line *out, struct list_reader *reader)
 	/* Under headings, the end of a range stands right beside its beginning. */
 	const size_t end = has_headings ? reader->number + 2 : line->n;
 	for (size_t i = reader->number + 1; i < end && i < line->n; i++) {
-		if (!reader->is_understood[i] && could_end_range(out->number, cell_at(reader, i)))
+		if (!reader->is_understood[i] && !reader->is_ignored[i] &&
+		    could_end_range(out->number, cell_at(reader, i)))
 			out->doubtful = line->fields[i].text;
 	}
 }
@@ -253,6 +281,19 @@ is_total(const struct list_reader *reader)
 			return true;
 	}
 	return false;
+}
+
+/* Whether a line has text only in ignored columns. */
+static bool
+is_remark(const struct list_reader *reader)
+{
+	const struct fields_record *line = &reader->table.line;
+
+	for (size_t i = 0; i < line->n; i++) {
+		if (!reader->is_ignored[i] && line->fields[i].text.len > 0)
+			return false;
+	}
+	return true;
 }
 
 /* Refuse a line if a cell that the list uses cannot be taken as it is (note.h). */
@@ -293,7 +334,9 @@ list_read(struct list_line *out, struct list_reader *reader, struct row_error *e
 		const bool is_heading =
 		    reader->is_at_start && !is_fault && count_digits(cell_at(reader, 0)) == 0;
 		reader->is_at_start = false;
-		if (is_heading || is_total(reader))
+		if (is_heading)
+			note_ignored(reader);
+		if (is_heading || is_remark(reader) || is_total(reader))
 			continue;
 		read_cells(out, reader);
 		return check_notes(reader, error);

@@ -3,7 +3,7 @@
  * Its numbers are in the column `number`. Without that heading they are in the first column, whose
  * first cell is a heading if it has no digits. A line that begins with # is a comment, unless that
  * is an error such as #N/A. Titles above the headings are skipped, and so is a line that has only a
- * word such as "Total" for a number.
+ * word such as "Total" for a number, or has text only under headings that begin with #.
  */
 #ifndef CSV_LIST_H
 #define CSV_LIST_H
@@ -18,6 +18,7 @@ struct list_reader {
 	/* The indexes of the columns `number`, `number_last` and `code`, or FIELDS_MAX. */
 	size_t number, last, code;
 	bool is_understood[FIELDS_MAX]; /* the column's heading rules out the end of a range */
+	bool is_ignored[FIELDS_MAX];    /* the column's heading begins with # */
 };
 
 /* The texts of an item are valid until the next one is read. */

@@ -358,7 +358,11 @@ class Table:
 
     def table_rows(self, title: list[Record], records: Iterator[Record]) -> Iterator[Row]:
         heading_line, headings = (0, self.layout.columns) if self.layout.columns else next(records)
-        keys = [heading_key(clean(heading)) for heading in headings]
+        names = list(map(clean, headings))
+        keys = list(map(heading_key, names))
+        ignored = {
+            i for i, name in enumerate(names) if name[:1] == "#" and name not in ERROR_VALUES
+        }
 
         @functools.cache
         def find(heading: str) -> int | None:
@@ -380,6 +384,8 @@ class Table:
             if line == self.unended_line:
                 check_last_row(line, cells, endings)
             endings.add((len(cells), cells[-1]))
+            if ignored and all(i in ignored for i, cell in enumerate(cells) if cell):
+                continue
             if len(cells) < width:
                 cells += [""] * (width - len(cells))
             elif any(cells[width:]):

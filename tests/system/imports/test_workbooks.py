@@ -466,6 +466,56 @@ class Columns(unittest.TestCase):
         for number in "+12015550110", "+12015550111":
             self.assertEqual(self.values(number, "status"), ["assigned"])
 
+    def forms(self, *rows):
+        """A table as CSV, and as a workbook."""
+        cells = [[cell or None for cell in row.split(",")] for row in rows]
+        return "\n".join(rows) + "\n", workbook(Numbers=cells)
+
+    def test_row_with_text_only_in_ignored_columns_is_empty(self):
+        rows = "+12165550100,1510,1", ",,2", ",,#N/A"
+        for heading, *words in (
+            ("#Line",),
+            ("Line", "--column", "Line=ignore"),
+            ("Line", "--column", "1=number,2=ocn,*=ignore", "--sync", "lines", "--dry-run"),
+        ):
+            for data in self.forms(f"Number,OCN,{heading}", *rows):
+                self.load(data, *words)
+            for data in self.forms(f"Number,OCN,{heading}", *rows, ",1510,4"):
+                said = self.load(data, *words, expect=1)
+                self.assertIn(":5:1: the number is missing", said)
+
+    def test_list_ignores_only_columns_with_a_number_sign(self):
+        self.load("number,ocn\n+12165550110,1510\n")
+        change = "set", "cnam=X", "--list"
+        for first in "Number", "Phone":
+            for data in self.forms(f"{first},#Line", "+12165550110,1", ",2", ",#N/A"):
+                self.ctl(data, *change)
+            for other in "Name", "#REF!":
+                said = self.ctl(f"{first},{other}\n+12165550110,\n,Ann\n", *change, expect=2)
+                self.assertIn(":3: the line has no number", said)
+        self.assertEqual(self.client.get("/v1/numbers/+12165550110")["cnam"], "X")
+
+    def test_list_refuses_two_columns_with_a_heading_that_it_uses(self):
+        for headings, name, *words in (
+            ("Number,Customer,,Number,Customer", "number", "release", "--list"),
+            ("DDI,Customer,,DDI", "number", "report", "--column", "DDI=number", "--compare"),
+            ("number,number_last,,Number last", "number_last", "release", "--list"),
+            ("number,code,,Code", "code", "release", "--list"),
+        ):
+            said = self.ctl(f"{headings}\n+12165550120,,,+12165550121\n", *words, expect=2)
+            self.assertRegex(said, f":1:.* the file has two columns '{name}'")
+        self.ctl("Number,Name,Name,#Number\n+12165550120,a,b,c\n", "show", "--list")
+
+    def test_remark_beyond_the_headings_of_a_workbook_can_be_ignored(self):
+        rows = "+12165550130,1510,,ask Ann", ",,,and Bob"
+        text, data = self.forms("number,ocn", *rows)
+        self.assertIn("a heading that begins with #", self.load(data, expect=1))
+        self.load(self.forms("number,ocn,,#", *rows)[1])
+        words = "--column", "1=number,2=ocn,*=Ignore"
+        self.assertIn("1 unchanged", self.load(data, *words))
+        # In a text file, a stray separator may have moved the cells that are in use.
+        self.assertIn("quote a cell", self.load(text, *words, expect=1))
+
     def test_separators_count_except_in_a_telephone_number(self):
         row = [(12015550120, "0,000"), 1510, (73071234, r"00000\-0000")]
         data = workbook(Numbers=[["number", "ocn", "zip"], row])
