@@ -170,6 +170,14 @@ is_reason(struct blob text)
 	return has_letter && n_characters > 1;
 }
 
+/* Whether a file is one carrier's inventory, in which "Reserved" may well name a customer. A
+ * numbering plan and an export have the column `ocn`, and a list of reservations has no values. */
+static bool
+is_inventory(const struct csv_reader *reader)
+{
+	return !csv_has_column(reader, CSV_OCN) && reader->n_values > 0 && !reader->options.is_sync;
+}
+
 /* Check a cell of the column `reserved`. A stored reason passes, so that an export loads. */
 static enum status
 check_reserved(const struct csv_reader *reader, const struct field *field, struct row_error *error)
@@ -179,12 +187,17 @@ check_reserved(const struct csv_reader *reader, const struct field *field, struc
 	uint8_t rdata[ATTRIBUTE_RDATA_MAX];
 
 	if (blob_is(field->text, "-") || text.len > ROW_TEXT_MAX - strlen("reserved=") ||
-	    is_reason(text))
+	    (is_reason(text) && !is_inventory(reader)))
 		return OK;
 	const struct request_rr rr = { .type = TYPE_TXT,
 		.rdata = { rdata, attribute_write(rdata, ATTRIBUTE_RESERVED, text) } };
 	if (is_stored(&check, false, &rr))
 		return OK;
+	if (is_reason(text))
+		return cell_fail(error, reader, field,
+		    "anybody could read this text: for your own stock, rename the column to a "
+		    "label such as 'my-reserved'. To bar all carriers from the number for a public "
+		    "reason, use a file with only 'number' and 'reserved'");
 	return cell_fail(error, reader, field,
 	    "expected the public reason why no carrier may have the number, such as 'emergency "
 	    "services', and not yes or no: for your own stock, use a label such as 'my-reserved'");

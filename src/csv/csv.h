@@ -74,6 +74,7 @@ struct csv_options {
 	 * `holder` if that is set, or else the carrier of the first row, or else `fallback`. An
 	 * empty cell removes its value. */
 	bool is_sheet;
+	bool is_sync; /* the file is a complete list that another system maintains */
 	/* Refuse a number that is one digit too short for its area. This check is slow. */
 	bool checks_areas;
 	/* Accept a range in `block_first` and `block_last` even if its numbers have a different

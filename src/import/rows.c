@@ -185,6 +185,7 @@ open_file(struct import *import)
 		.fallback = import->sole_carrier[0] != '\0' ? import->sole_carrier : NULL,
 		.column_map = import->options.column_map,
 		.is_sheet = import->options.kind == IMPORT_SHEET,
+		.is_sync = import_is_sync(import),
 		.checks_areas = import->options.ocn != NULL || import->options.kind == IMPORT_SHEET,
 		.sets_lengths = !is_by_carrier && import->options.kind != IMPORT_SHEET,
 		.rows_max = is_by_carrier ? CARRIER_ROWS_MAX : UINT32_MAX,
@@ -312,6 +313,27 @@ check_holder(struct import *import, const struct row *row, struct blob ocn)
 	return false;
 }
 
+/* Check that a row does not both reserve a number and give it private values. The rules refuse that
+ * too, but blame a reservation that does not exist yet. */
+static bool
+check_unsubscribed(struct import *import, const struct row *row)
+{
+	if (import->options.is_raw || import->options.forces || import_is_by_carrier(import) ||
+	    import->options.kind == IMPORT_SHEET || !row_reserves(row) ||
+	    subject_of(row->name).is_block)
+		return true;
+	for (size_t i = 0; i < row->n; i++) {
+		const struct request_rr *rr = &row->records[i].rr;
+		if (rr->rclass != CLASS_IN || owner_scope(rr->owner) != SCOPE_WHOIS)
+			continue;
+		import_refuse(import, row, row->records[i].at, ERROR_CODE_RESERVED,
+		    "a reserved number has no subscriber or labels: empty this cell or 'reserved'. "
+		    "For your own stock, rename 'reserved' to a label such as 'my-reserved'");
+		return false;
+	}
+	return true;
+}
+
 /* --- the file */
 
 /* Note the carrier of a row in import->carriers. If the file gives a carrier several names, the
@@ -351,7 +373,8 @@ add_row(struct import *import, struct arena *arena, const struct row *row)
 
 	if (!row->is_delete)
 		(void)row_ocn(row, &ocn);
-	if (!check_digits(import, row) || !check_holder(import, row, ocn))
+	if (!check_digits(import, row) || !check_holder(import, row, ocn) ||
+	    !check_unsubscribed(import, row))
 		return;
 	subject_index_add(&import->names, (struct subject_entry){ key, import->rows.len });
 	spool_add(&import->rows, arena, row, 0);

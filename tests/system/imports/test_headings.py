@@ -170,6 +170,41 @@ class Headings(unittest.TestCase):
         self.assertEqual({self.holder(number), self.holder(self.block + "0200")}, {None})
         self.assertEqual(self.send("number,ocn,reserved\n+1206555*,A,\n+12065550100,,tests\n"), "")
 
+    def test_an_inventory_does_not_publish_for_whom_a_number_is_reserved(self):
+        text = "Number,Customer,Route,Reserved\n+12185550110,Old,sip:a@pbx.example,\n"
+        text += "+12185550111,,,Jane Doe\n"
+        for kind in "plain", "ocn", "sheet":
+            with self.subTest(kind):
+                self.assertIn("'my-reserved'", self.send(text, kind, confirms=False))
+        self.assertNotIn("Jane", str(self.boss.get("/v1/numbers/+12185550111")))
+        text = "number,ocn,reserved\n+12185550112,,Jane Doe\n"
+        self.assertIn("'my-reserved'", self.send(text, "sheet", confirms=False))
+        self.assertEqual(self.send("number,ocn,route,reserved\n+12185550113,,,tests\n"), "")
+        self.assertEqual(self.send("number,route,reserved\n+12185550114,,tests\n", "sync"), "")
+
+    def test_a_row_cannot_both_reserve_a_number_and_name_its_subscriber(self):
+        for kind, column in itertools.product(("plain", "sync"), ("customer", "my-account")):
+            with self.subTest(kind=kind, column=column):
+                said = self.send(f"number,ocn,{column},reserved\n+12175550100,,Ann,tests\n", kind)
+                self.assertIn("a reserved number has no subscriber", said)
+
+    def test_a_reservation_may_have_a_route(self):
+        text = "number,ocn,route,reserved\n+12175550101,,sip:a@pbx.example,tests\n"
+        self.assertEqual(self.send(text), "")
+
+    def test_only_a_row_with_its_own_carrier_overrides_a_reservation_unasked(self):
+        self.ctl("reserve", "+12195550111", "+12195550112", "+1219911*", "--reason", "tests")
+        for number, query in ("12195550111", "force=true"), ("12199110000", "take_over=true"):
+            with self.subTest(number):
+                text = f"Number,Customer,Route\n+{number},Bob,sip:b@pbx.example\n"
+                self.assertIn("is reserved (tests)", self.send(text, "ocn"))
+                self.assertIsNone(self.holder(number))
+                self.assertEqual(self.send(text, "ocn", query), "")
+                self.assertEqual(self.holder(number), "A")
+        self.assertIn("is reserved (tests)", self.send("number\n+12199111*\n", "ocn"))
+        self.assertEqual(self.send("number,ocn\n+12195550112,A\n+12199110001,A\n"), "")
+        self.assertEqual({self.holder("12195550112"), self.holder("12199110001")}, {"A"})
+
     def test_a_refusal_names_its_cause(self):
         text = f"Number,ocn\n+{self.block}0100,River Cable\n"
         self.assertIn("no carrier has this name", self.send(text))
