@@ -13,11 +13,16 @@
 /* A worksheet's CSV has these letters (src/workbook/README.md). */
 enum note_kind {
 	NOTE_NONE = 0,
-	NOTE_ERROR = 'e',    /* the cell of a text file is an error value, which the text repeats */
-	NOTE_REFUSED = 'r',  /* the text says why the workbook's cell cannot be read */
-	NOTE_REPEATED = 'm', /* it has the value of a merged cell above, whose range the text is */
-	NOTE_COVERED = 'c',  /* it is empty, and belongs to a merged cell further left; likewise */
-	NOTE_SEPARATED = 's', /* the text is the cell's number without its format's separators */
+	/* The cell of a text file is an error value, such as #N/A. The note's text repeats it. */
+	NOTE_ERROR = 'e',
+	/* The workbook's cell cannot be read. The note's text says why. */
+	NOTE_REFUSED = 'r',
+	/* The cell repeats the value of a merged cell above. The note's text is the range. */
+	NOTE_REPEATED = 'm',
+	/* A merged cell further left covers this empty cell. The note's text is the range. */
+	NOTE_COVERED = 'c',
+	/* The cell's format separates its digits. The note's text is the bare number. */
+	NOTE_SEPARATED = 's',
 };
 
 struct note {

@@ -32,7 +32,8 @@ struct source {
 	uint32_t column; /* the column of the next byte, in characters, from 1 */
 	int error; /* errno after SOURCE_FAILED; EILSEQ for bytes that are not in `encoding` */
 	char encoding[SOURCE_ENCODING_MAX + 1]; /* the name of the file's encoding */
-	bool is_worksheet; /* it is the CSV of a workbook, whose cells may have notes (note.h) */
+	/* The source is a converted worksheet, whose cells may have notes (note.h). */
+	bool is_worksheet;
 
 	/* private: these are set if the file is converted from another encoding than UTF-8. */
 	iconv_t converter;

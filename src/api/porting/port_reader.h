@@ -24,8 +24,8 @@ struct port_reader {
 	struct service *service;
 	struct arena *arena; /* holds all that is read */
 	bool sees_all;
-	char ocn[OCN_TEXT];   /* the caller's, if it is a carrier */
-	struct tn subscriber; /* the caller's number, if it is a subscriber */
+	char ocn[OCN_TEXT];   /* empty unless the caller is a carrier */
+	struct tn subscriber; /* empty unless the caller is a subscriber */
 	uint64_t last_slot;   /* a subscriber's orders are searched up to this slot */
 	/* port_reader_begin sets the following members. */
 	/* An order from before this slot is that of an earlier carrier with the caller's code. */

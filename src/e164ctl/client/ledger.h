@@ -10,7 +10,7 @@
 
 /* What a call has done to the registry. A later value outweighs an earlier one. */
 enum ledger_entry {
-	LEDGER_NOTHING, /* it only read, was refused, or never reached a registrar */
+	LEDGER_NOTHING, /* The call only read, was refused, or never reached a registrar. */
 	LEDGER_MADE,
 	LEDGER_UNKNOWN,
 	/* Long work has broken off, and the user has been told what is known of it. */
